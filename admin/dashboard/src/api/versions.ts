@@ -47,17 +47,17 @@ export function useReadAtOpening<T>(read: () => Promise<T>): Promise<T> {
   return result;
 }
 
-/** Fails if a secret below a key of the configuration has changed since the form opened. */
-export type SecretsCheck = (key: string) => Promise<void>;
+/** Fails if a secret below one of these keys of the configuration has changed since the form opened. */
+export type SecretsCheck = (...keys: string[]) => Promise<void>;
 
 /** A form sees only the masks of secrets, so it must look for their changes in the revisions. */
 export function useSecretsCheck(): SecretsCheck {
   const opened = useReadAtOpening(() => call("GET /configuration/revisions", { query: { limit: 1 } }));
-  return async (key) => {
+  return async (...keys) => {
     const known = (await opened).items[0]?.number ?? 0;
     const { items } = await call("GET /configuration/revisions");
     const changes = items.filter((revision) => revision.number > known).flatMap((revision) => revision.changes);
-    if (changes.some((change) => change.key.startsWith(`${key}.`) && change.before === change.after)) {
+    if (changes.some((change) => keys.some((key) => change.key.startsWith(`${key}.`)) && change.before === change.after)) {
       throw changedMeanwhile();
     }
   };

@@ -33,6 +33,7 @@ import { ReleaseButtons } from "./session-release";
 import { SubscriptionList } from "./subscription-list";
 import { explainLink } from "./explain-link";
 import { QueueMessages } from "./queue-messages";
+import { SharedBacklogWarning } from "./shared-backlogs";
 
 const EVERY_MILLIS = 5_000;
 
@@ -218,6 +219,7 @@ function removeSession(client: ClientOf): Promise<boolean> {
         <p class="quiet">{client.connected ? words.removeConnected : words.removeAway}</p>
       </div>
     ),
+    warning: <SharedBacklogWarning clientId={clientId} />,
     verb: words.removeSession,
     done: words.removed,
     act: () => call("DELETE /clients/{clientId}", { path: { clientId }, query: { session: true } }),

@@ -9,6 +9,7 @@ import { at } from "../route";
 import { t } from "../text";
 import { bytes, dateTime, duration, num } from "../text/format";
 import { Button, Card, type Column, confirm, cut, Dialog, Facts, List, Name, Notice, State } from "../ui";
+import { SharedBacklogWarning } from "./shared-backlogs";
 
 const REFRESH_MILLIS = 5_000;
 
@@ -162,6 +163,7 @@ function confirmDeletion(queue: LongQueue): Promise<boolean> {
   return confirm({
     title: words.deleteQueue,
     text: <p>{text(cut(nameOf(queue)), num(queue.messages))}</p>,
+    warning: hasSession(queue) && <SharedBacklogWarning clientId={name} />,
     verb: t().telemetry.delete,
     done: words.deleted,
     act: () =>

@@ -7,6 +7,7 @@ import { usePaged } from "../api/use";
 import { at, setQuery } from "../route";
 import { t } from "../text";
 import { A, Button, type Column, Command, confirm, cut, Empty, List, Name } from "../ui";
+import { SharedBacklogWarning } from "./shared-backlogs";
 
 /** Subscriptions of one client, or of all that the API knows. */
 export function SubscriptionList({
@@ -130,6 +131,7 @@ function unsubscribe({ clientId, filter }: Subscription): Promise<boolean> {
   return confirm({
     title: words.unsubscribeTitle,
     text: <p>{words.unsubscribeText(cut(filter), cut(clientId))}</p>,
+    warning: <SharedBacklogWarning clientId={clientId} filter={filter} />,
     verb: words.unsubscribe,
     done: words.unsubscribed,
     act: () => call("DELETE /clients/{clientId}/subscriptions", { path: { clientId }, query: { filter } }),

@@ -156,7 +156,7 @@ export class TopicTree {
   #seconds = 0;
   /** Nodes whose rate may change. */
   readonly #lively = new Set<TopicNode>();
-  /** When the values that came from the retained messages expire. */
+  /** When the retained messages expire. */
   readonly #expiries = new Map<TopicNode, number>();
   /** Somebody has opened or closed a row: none is any more without being asked. */
   #asked = false;
@@ -195,7 +195,7 @@ export class TopicTree {
     };
     this.#keep(node, { ...recorded, cut: isCut });
     node.showsRetained = (told.retain || !!told.publishedRetained) && told.payload !== "";
-    const expiry = told.retain ? told.properties?.messageExpirySeconds : null;
+    const expiry = node.showsRetained ? told.properties?.messageExpirySeconds : null;
     if (typeof expiry === "number") {
       this.#expiries.set(node, at + expiry * 1_000);
     } else {

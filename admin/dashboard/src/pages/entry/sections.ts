@@ -60,7 +60,8 @@ export async function change(section: Section, before: Saved | null, after: Save
   if (at < 0) {
     throw changedMeanwhile();
   }
-  await checkSecrets?.(`${section}.${list ? at : name}`);
+  // A revision names the secrets of a list's entry by its name or by its index.
+  await checkSecrets?.(`${section}.${name}`, ...(list ? [`${section}.${at}`] : []));
   if (!before && !list && entries.some((one) => one.name === name)) {
     throw conflict(t().telemetry.nameTaken);
   }

@@ -64,7 +64,7 @@ function TopicChoice({ isBusy, problem, onChoose, onClose }: ChoiceProps): JSX.E
     2_000,
   );
   return (
-    <form class="form" onSubmit={submitting(() => onChoose(filter))}>
+    <form class="form" onSubmit={submitting(() => onChoose(filter.trim()))}>
       <TextField label={words.topic} hint={words.topicHint} mono value={filter} onInput={setFilter} required />
       <Unanswered of={seen} known={seen.known} />
       {seen.known && seen.items.length === 0 && <p class="quiet">{words.noTopics}</p>}

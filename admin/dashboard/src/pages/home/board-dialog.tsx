@@ -29,6 +29,7 @@ export function BoardDialog({ filter, onClose }: { filter: string; onClose: () =
     await editOrCreateBoard(name, (before) => ({ tiles: withDevices(before, devices).tiles }));
     go(at("/boards/:name", { name }));
   });
+  const inactive = asked.data?.items.filter((device) => device.ghost).length ?? 0;
   const lacksHistory = asked.data?.items.some((device) =>
     device.entities.some((one) => !one.minor && one.recordable && !one.history),
   );
@@ -38,6 +39,7 @@ export function BoardDialog({ filter, onClose }: { filter: string; onClose: () =
         <p>{words.makeBoardText}</p>
         <Unanswered of={asked} known={!!asked.data} />
         {lacksHistory && <Notice tone="warn">{words.lacksHistory}</Notice>}
+        {inactive > 0 && <Notice>{words.inactiveLeftOut(num(inactive))}</Notice>}
         {proposed.omittedDevices > 0 && (
           <Notice tone="warn">{words.boardFull(num(TILES_MAX), num(proposed.omittedDevices))}</Notice>
         )}

@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import { Play } from "lucide";
-import { call, send } from "../../api/call";
+import { send } from "../../api/call";
 import type { Measurement, SqlResult } from "../../api/types";
 import { useAction } from "../../api/use";
 import { query, setQuery } from "../../route";
@@ -24,7 +24,8 @@ export function Sql({ measurements }: { measurements: readonly Measurement[] }) 
       save(await response.blob(), `history.${format}`);
     } else {
       setResult(null);
-      setResult(await call("POST /history/sql", { body: { sql } }));
+      const response = await send("POST /history/sql", { body: { sql } });
+      setResult(JSON.parse(await response.text(), withAllDigits) as SqlResult);
     }
   });
   return (
@@ -65,6 +66,11 @@ export function Sql({ measurements }: { measurements: readonly Measurement[] }) 
       {result && <Result of={result} />}
     </>
   );
+}
+
+/** Keeps an integer as text if a JavaScript number would round it. */
+function withAllDigits(_: string, value: unknown, context?: { source?: string }): unknown {
+  return Number.isInteger(value) && !Number.isSafeInteger(value) ? (context?.source ?? value) : value;
 }
 
 function Result({ of: { columns, rows } }: { of: SqlResult }) {

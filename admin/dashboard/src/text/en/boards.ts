@@ -40,6 +40,7 @@ export const boards = {
   makeBoard: "Create board",
   makeBoardText:
     "Adds a card for each listed device, with its controls and main values, grouped by room. Existing tiles are kept.",
+  inactiveLeftOut: (devices: string): string => `Inactive devices are left out: ${devices}.`,
   lacksHistory: "Some values are not recorded. Viewers and read-only links see only recorded values.",
   boardFull: (tiles: string, devices: string): string =>
     `A board holds up to ${tiles} tiles. Devices that do not fit: ${devices}. Search for a room or a name first to create several boards.`,

@@ -118,6 +118,8 @@ export const clients = {
   subscriptionId: "Identifier",
   unsubscribe: "Unsubscribe",
   unsubscribeTitle: "Remove this subscription?",
+  lastMember: (filter: string, messages: string) =>
+    `This client is the last persistent member of ${filter}. Unless another member is connected, the group’s queued messages (${messages}) are deleted too.`,
   unsubscribeText: (filter: string, id: string) =>
     `${id} will no longer receive messages on ${filter}. MQTT has no way to notify the client. The client can subscribe again.`,
   unsubscribed: "The subscription has been removed",

@@ -27,7 +27,7 @@ export const diagnostics = {
   connectVerdicts: { allowed: "The client could connect.", denied: "The client would be refused." },
   pastVerdicts: {
     delivered: "The message was delivered.",
-    queued: "The message was queued. No client received it immediately.",
+    queued: "The message was queued. Subscribers get it from their queues, at once if they are connected.",
     "no-subscriber": "No client received the message, because no subscription matched.",
     denied: "The message was refused.",
     dropped: "The message was dropped.",

@@ -306,7 +306,7 @@ export const system = {
   lasted: "Duration",
   threshold: "Threshold",
   firstValue: (value: string) => `${value} at the start`,
-  lastValue: (value: string) => `${value} at the end`,
+  lastValue: (value: string) => `${value} before it cleared`,
   against: (value: string, threshold: string) => `${value}, threshold ${threshold}`,
   certificate: {
     names: "Certificate for",

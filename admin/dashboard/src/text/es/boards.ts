@@ -40,6 +40,7 @@ export const boards: Text["boards"] = {
   makeBoard: "Crear un tablero",
   makeBoardText:
     "Añade una tarjeta por cada dispositivo listado, con sus controles y valores principales, por habitación. Los mosaicos existentes se conservan.",
+  inactiveLeftOut: (devices) => `Dispositivos inactivos que se omiten: ${devices}.`,
   lacksHistory:
     "Algunos valores no se registran. Los lectores y los enlaces de solo lectura solo ven los valores registrados.",
   boardFull: (tiles: string, devices: string): string =>

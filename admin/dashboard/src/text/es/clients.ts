@@ -117,6 +117,8 @@ export const clients: typeof English = {
   subscriptionId: "Identificador",
   unsubscribe: "Cancelar la suscripción",
   unsubscribeTitle: "¿Eliminar esta suscripción?",
+  lastMember: (filter, messages) =>
+    `Este cliente es el último miembro persistente de ${filter}. Si no hay otro miembro conectado, también se eliminan los mensajes en cola del grupo (${messages}).`,
   unsubscribeText: (filter, id) =>
     `${id} deja de recibir mensajes en ${filter}. MQTT no permite avisar al cliente. Puede volver a suscribirse.`,
   unsubscribed: "La suscripción se ha eliminado",

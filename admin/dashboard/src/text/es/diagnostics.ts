@@ -30,7 +30,7 @@ export const diagnostics: typeof English = {
   connectVerdicts: { allowed: "El cliente podría conectarse.", denied: "El cliente sería rechazado." },
   pastVerdicts: {
     delivered: "El mensaje se entregó.",
-    queued: "El mensaje se puso en cola. Ningún cliente lo recibió de inmediato.",
+    queued: "El mensaje se puso en cola. Los suscriptores lo reciben desde su cola, de inmediato si están conectados.",
     "no-subscriber": "Ningún cliente recibió el mensaje, porque ninguna suscripción coincidía.",
     denied: "El mensaje se rechazó.",
     dropped: "El mensaje se descartó.",

@@ -310,7 +310,7 @@ export const system: typeof English = {
   lasted: "Duración",
   threshold: "Umbral",
   firstValue: (value) => `${value} al inicio`,
-  lastValue: (value) => `${value} al final`,
+  lastValue: (value) => `${value} antes del final`,
   against: (value, threshold) => `${value}, umbral ${threshold}`,
   certificate: {
     names: "Certificado para",

@@ -41,6 +41,7 @@ export const boards: Text["boards"] = {
   makeBoard: "Créer un tableau",
   makeBoardText:
     "Ajoute une carte par appareil listé, avec ses commandes et ses valeurs principales, pièce par pièce. Les tuiles existantes sont conservées.",
+  inactiveLeftOut: (devices) => `Appareils inactifs qui sont omis\u00a0: ${devices}.`,
   lacksHistory:
     "Certaines valeurs ne sont pas enregistrées. Les lecteurs et les liens en lecture seule ne voient que les valeurs enregistrées.",
   boardFull: (tiles: string, devices: string): string =>

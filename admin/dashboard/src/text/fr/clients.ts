@@ -122,6 +122,8 @@ export const clients: typeof English = {
   subscriptionId: "Identifiant",
   unsubscribe: "Désabonner",
   unsubscribeTitle: "Supprimer cet abonnement ?",
+  lastMember: (filter, messages) =>
+    `Ce client est le dernier membre persistant de ${filter}. Si aucun autre membre n’est connecté, les messages en file du groupe (${messages}) sont aussi supprimés.`,
   unsubscribeText: (filter, id) =>
     `${id} ne reçoit plus les messages sur ${filter}. MQTT ne permet pas d’en avertir le client. Il peut se réabonner.`,
   unsubscribed: "L’abonnement a été supprimé",

@@ -31,7 +31,7 @@ export const diagnostics: typeof English = {
   connectVerdicts: { allowed: "Le client pourrait se connecter.", denied: "Le client serait refusé." },
   pastVerdicts: {
     delivered: "Le message a été distribué.",
-    queued: "Le message a été mis en file d’attente. Aucun client ne l’a reçu immédiatement.",
+    queued: "Le message a été mis en file d’attente. Les abonnés le reçoivent depuis leur file, aussitôt s’ils sont connectés.",
     "no-subscriber": "Aucun client n’a reçu le message, car aucun abonnement ne correspondait.",
     denied: "Le message a été refusé.",
     dropped: "Le message a été écarté.",

@@ -309,7 +309,7 @@ export const system: typeof English = {
   lasted: "Durée",
   threshold: "Seuil",
   firstValue: (value) => `${value} au début`,
-  lastValue: (value) => `${value} à la fin`,
+  lastValue: (value) => `${value} avant la fin`,
   against: (value, threshold) => `${value}, seuil ${threshold}`,
   certificate: {
     names: "Certificat pour",

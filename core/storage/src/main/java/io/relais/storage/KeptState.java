@@ -81,6 +81,10 @@ public interface KeptState {
   /// The queues of the `$share` subscriptions with this group name.
   List<StoredQueue> groupQueues(String group);
 
+  /// The queues with messages of the `$share` subscriptions whose only stored member is this
+  /// client.
+  List<StoredQueue> queuesEndingWith(String clientId);
+
   /// Sets the tenants whose usage is tracked from now on, keyed by their topic prefixes. Adding a
   /// tenant requires a scan of all sessions and of the tenant's retained messages.
   void countFor(Map<String, MountUsage> byPrefix);

@@ -233,6 +233,14 @@ final class SharedQueues {
         .toList();
   }
 
+  List<StoredQueue> endingWith(String clientId) {
+    return all.values().stream()
+        .filter(group -> !group.isNamed() && group.queue.count() > 0)
+        .filter(group -> group.members.size() == 1 && group.members.get(clientId) != null)
+        .map(StoredQueue::of)
+        .toList();
+  }
+
   /// Returns the depths of up to `limit` queues: first those of `$queue` filters, then those of
   /// `$share` subscriptions, oldest first.
   List<KeptState.Depth> depths(int limit) {

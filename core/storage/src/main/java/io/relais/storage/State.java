@@ -764,6 +764,11 @@ public final class State implements KeptState, AutoCloseable {
   }
 
   @Override
+  public List<StoredQueue> queuesEndingWith(String clientId) {
+    return sharedQueues.endingWith(clientId);
+  }
+
+  @Override
   public void countFor(Map<String, MountUsage> byPrefix) {
     var added = new MountUsages();
     added.byPrefix.putAll(byPrefix);

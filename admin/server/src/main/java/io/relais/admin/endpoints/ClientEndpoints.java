@@ -6,6 +6,7 @@ import io.relais.api.QueuedMessage;
 import io.relais.api.ReleasedSessions;
 import io.relais.api.Role;
 import io.relais.api.SessionRelease;
+import io.relais.api.SharedBacklog;
 import io.relais.api.Subscription;
 import io.relais.broker.access.AddressRange;
 import io.relais.broker.administration.Administration;
@@ -24,16 +25,20 @@ import io.relais.rest.ListOrder;
 import io.relais.rest.NodeAnswers;
 import io.relais.rest.NodeScope;
 import io.relais.rest.Operations;
+import io.relais.rest.Pages;
 import io.relais.runtime.problem.ApiException;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.Command;
 import io.relais.storage.Outcome;
 import io.relais.storage.SessionUser;
+import io.relais.storage.StoredQueue;
 import io.relais.storage.StoredSubscription;
 import java.net.SocketAddress;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -114,6 +119,13 @@ public final class ClientEndpoints {
             "List the queued messages of a session, in order")
         .givesPageOf(QueuedMessage.class)
         .handler(this::queue);
+    operations
+        .get(
+            "/api/v1/clients/{clientId}/shared-backlogs",
+            Role.OPERATOR,
+            "List the queues of the shared groups whose last persistent member is this client")
+        .givesPageOf(SharedBacklog.class)
+        .handler(this::sharedBacklogs);
     operations
         .delete(
             "/api/v1/sessions/{clientId}/owner",
@@ -301,6 +313,16 @@ public final class ClientEndpoints {
     existing(clientId);
     return new QueuePages(broker.store())
         .read(call, (from, limit) -> broker.clients().queue(clientId, from, limit));
+  }
+
+  private Items<SharedBacklog> sharedBacklogs(Call call) {
+    var backlogs = new TreeMap<String, SharedBacklog>();
+    for (StoredQueue queue :
+        BrokerAnswers.await(broker.queues().endingWith(call.path("clientId")))) {
+      String filter = Objects.requireNonNull(queue.filter()).text();
+      backlogs.put(filter, new SharedBacklog(filter, queue.messages()));
+    }
+    return Pages.of(backlogs.navigableKeySet(), call, backlogs::get);
   }
 
   private Items<Subscription> subscriptions(Call call) {

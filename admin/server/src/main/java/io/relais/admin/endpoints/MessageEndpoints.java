@@ -122,8 +122,7 @@ public final class MessageEndpoints {
       QuorumCheck.require(broker.store());
     }
     Audience found = audience.of(topic);
-    Deliveries deliveries =
-        isDelayed ? null : Deliveries.of(broker, found, topic, qos, null).withMessage(message);
+    Deliveries deliveries = isDelayed ? null : Deliveries.of(broker, found, message, null);
     AckLevel level = BrokerAnswers.await(broker.messages().publish(message));
     return deliveries == null
         ? new PublishResult(0, level.label(), found.missing(), "delayed", 0)

@@ -185,6 +185,11 @@ public final class NamedQueues {
     return adminExecutor.queryState(state -> state.groupQueues(group));
   }
 
+  /// See [io.relais.storage.KeptState#queuesEndingWith].
+  public CompletableFuture<List<StoredQueue>> endingWith(String clientId) {
+    return adminExecutor.queryState(state -> state.queuesEndingWith(clientId));
+  }
+
   /// Returns the number of connected clients, on all nodes, that subscribe to this queue.
   public int consumers(SubscriptionFilter queue) {
     SharedGroup localGroup = tree.group(queue);

@@ -180,7 +180,7 @@ public final class Bans implements AutoCloseable {
     Entry existing = entries.get(Name.of(ban));
     if (existing != null && !existing.isOver(now)) {
       throw ApiException.conflict(
-          "The %s '%s' is already banned, by %s"
+          "The %s '%s' is already banned (ban ID %s)"
               .formatted(ban.kind().label(), ban.value(), existing.id()));
     }
     if (isFull(now)) {

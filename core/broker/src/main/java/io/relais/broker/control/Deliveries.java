@@ -20,19 +20,15 @@ import org.jspecify.annotations.Nullable;
 /// Predicts what each subscriber would get of a message that the broker has accepted.
 ///
 /// @param groups the state of each shared group in `recipients`
+/// @param message the message, with the QoS that it is delivered with at most
 /// @param publisher the publisher's client ID, or null if no client publishes the message
-/// @param message the message, or null if its contents are unknown
 public record Deliveries(
-    Audience recipients,
-    Map<String, Group> groups,
-    String topic,
-    int qos,
-    @Nullable String publisher,
-    @Nullable Message message) {
-
+    Audience recipients, Map<String, Group> groups, Message message, @Nullable String publisher) {
   /// @param hasReader whether a connected member may read the topic
   /// @param queues whether the group keeps the message for a member that may read it
-  public record Group(boolean hasMember, boolean hasReader, boolean queues) {}
+  /// @param isTooLarge whether the message exceeds the Maximum Packet Size of every connected
+  ///   member
+  public record Group(boolean hasMember, boolean hasReader, boolean queues, boolean isTooLarge) {}
 
   private enum Fate {
     SENT("delivered"),
@@ -50,7 +46,9 @@ public record Deliveries(
   }
 
   public static Deliveries of(
-      Administration broker, Audience recipients, String topic, int qos, @Nullable String by) {
+      Administration broker, Audience recipients, Message published, @Nullable String by) {
+    String topic = published.topic();
+    Message message = published.withQos(broker.messages().qosOf(topic, published.qos()));
     Map<String, Group> groups = new HashMap<>();
     if (!recipients.groups().isEmpty()) {
       List<SubscriptionFilter> queues =
@@ -62,15 +60,20 @@ public record Deliveries(
         List<String> local = broker.queues().localConsumers(group);
         int denied =
             BrokerAnswers.await(broker.subscriptions().withoutPermission(local, topic)).size();
-        groups.put(text, new Group(members > 0, members > denied, queues.contains(group)));
+        long tooSmall =
+            BrokerAnswers.await(broker.subscriptions().packetBytesMax(local)).values().stream()
+                .filter(bytesMax -> isTooLarge(message, message.qos(), bytesMax))
+                .count();
+        boolean isTooLarge = members > 0 && members == tooSmall;
+        groups.put(
+            text, new Group(members > 0, members > denied, queues.contains(group), isTooLarge));
       }
     }
-    return new Deliveries(recipients, groups, topic, broker.messages().qosOf(topic, qos), by, null);
+    return new Deliveries(recipients, groups, message, by);
   }
 
-  /// Returns the prediction for a message whose size is known.
-  public Deliveries withMessage(Message known) {
-    return new Deliveries(recipients, groups, topic, qos, publisher, known);
+  private static boolean isTooLarge(Message message, int qos, @Nullable Integer bytesMax) {
+    return bytesMax != null && PublishSize.of(message, qos, QueueEntry.NO_IDS) > bytesMax;
   }
 
   /// Returns `delivered`, `queued`, `dropped` or `no-subscriber`.
@@ -98,7 +101,8 @@ public record Deliveries(
   /// Returns a step of an explanation for each recipient.
   public List<Step> steps() {
     if (recipients.count() == 0) {
-      return List.of(new Step("match", "no-subscriber", "no subscription matches '" + topic + "'"));
+      return List.of(
+          new Step("match", "no-subscriber", "no subscription matches '" + message.topic() + "'"));
     }
     List<Step> steps = new ArrayList<>();
     steps.add(
@@ -126,7 +130,7 @@ public record Deliveries(
     boolean isPublisher = subscriber.clientId().equals(publisher);
     return subscriber.matches().stream()
         .filter(match -> !(isPublisher && match.noLocal()))
-        .mapToInt(match -> Math.min(qos, match.qos()))
+        .mapToInt(match -> Math.min(message.qos(), match.qos()))
         .max()
         .orElse(-1);
   }
@@ -139,10 +143,7 @@ public record Deliveries(
     if (subscriber.heldBack()) {
       return Fate.DENIED;
     }
-    Integer bytesMax = subscriber.packetBytesMax();
-    if (message != null
-        && bytesMax != null
-        && PublishSize.of(message, given, QueueEntry.NO_IDS) > bytesMax) {
+    if (isTooLarge(message, given, subscriber.packetBytesMax())) {
       return Fate.TOO_LARGE;
     }
     if (subscriber.connected() && !(subscriber.stalled() && given > 0)) {
@@ -153,11 +154,14 @@ public record Deliveries(
 
   private Fate fate(String filter) {
     Group group = requireNonNull(groups.get(filter));
-    if (group.hasReader) {
+    if (group.hasReader && !group.isTooLarge) {
       return Fate.SENT;
     }
-    if (qos > 0 && group.queues) {
+    if (message.qos() > 0 && group.queues) {
       return Fate.QUEUED;
+    }
+    if (group.isTooLarge) {
+      return Fate.TOO_LARGE;
     }
     return group.queues && !group.hasMember ? Fate.OFFLINE : Fate.DENIED;
   }
@@ -195,17 +199,20 @@ public record Deliveries(
 
   private Step step(String group) {
     Fate fate = fate(group);
-    String reason =
-        requireNonNull(groups.get(group)).hasMember
-            ? "no connected member may read this topic"
-            : "no member is connected";
+    Group state = requireNonNull(groups.get(group));
+    String withMember =
+        state.isTooLarge
+            ? "it exceeds the Maximum Packet Size of the connected members"
+            : "no connected member may read this topic";
+    String reason = state.hasMember ? withMember : "no member is connected";
     String detail =
         switch (fate) {
           case SENT -> "sent to one member of '" + group + "'";
           case QUEUED -> "queued for '" + group + "': " + reason;
           case OFFLINE ->
               "not queued for '" + group + "': " + reason + ", and QoS 0 messages are not stored";
-          case NO_LOCAL, TOO_LARGE, DENIED ->
+          case TOO_LARGE -> "not sent to '" + group + "': " + reason;
+          case NO_LOCAL, DENIED ->
               "not sent to '" + group + "': no member that could get it may read this topic";
         };
     return new Step("shared-group", fate.outcome, detail);

@@ -30,6 +30,7 @@ import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.protocol.Topics;
 import io.relais.runtime.problem.ApiException;
+import io.relais.storage.Message;
 import io.relais.storage.SessionUser;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -421,7 +422,8 @@ public final class Explainer {
       steps.add(new Step("topic", "kept", "raised to QoS 1 (mqtt.topic-options)"));
     }
     Audience recipients = audience.apply(topic);
-    var deliveries = Deliveries.of(broker, recipients, topic, qos, publisher);
+    Message smallest = Message.of(topic, new byte[0], qos, false);
+    var deliveries = Deliveries.of(broker, recipients, smallest, publisher);
     steps.addAll(deliveries.steps());
     steps.addAll(extraSteps.apply(topic));
     return new Explanation(deliveries.outcome(), steps, recipients.missing());

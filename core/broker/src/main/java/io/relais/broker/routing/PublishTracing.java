@@ -87,7 +87,7 @@ public final class PublishTracing {
     offlineSubscribers(trace, route);
     if (stored && (route.hasPersistents() || Math.min(trace.qos(), route.durableQosMax()) > 0)) {
       trace.queued();
-      queues(route, trace);
+      queues(route, trace, true);
     }
     return trace;
   }
@@ -244,6 +244,11 @@ public final class PublishTracing {
   /// Records in the trace which session queues the message goes to. The message has just been
   /// submitted to the store, so a query for the matching sessions finds the same queues.
   public void queues(Route route, @Nullable MessageTrace trace) {
+    queues(route, trace, false);
+  }
+
+  /// @param withGroups true if [#stored] is not called for this message
+  private void queues(Route route, @Nullable MessageTrace trace, boolean withGroups) {
     if (trace != null && route.durableQosMax() >= 0) {
       // The store does not know what the members of a group with clean sessions may read.
       boolean hasOtherReaders =
@@ -252,7 +257,12 @@ public final class PublishTracing {
       loop.lane()
           .look(
               state -> state.matching(trace.topic()),
-              matching -> queues(matching, hasOtherReaders, trace));
+              matching -> {
+                queues(matching, hasOtherReaders, trace);
+                if (withGroups && trace.qos() > 0) {
+                  groupQueues(matching.readableGroups(), trace);
+                }
+              });
     }
   }
 
@@ -319,6 +329,12 @@ public final class PublishTracing {
         .toString();
   }
 
+  private static void groupQueues(List<SubscriptionFilter> groups, MessageTrace trace) {
+    for (SubscriptionFilter group : groups) {
+      trace.add("shared-group", "queued", "added to the queue of '" + group.text() + "'");
+    }
+  }
+
   /// Records the store's response.
   public static void stored(@Nullable MessageTrace trace, Outcome outcome) {
     if (trace == null) {
@@ -331,12 +347,7 @@ public final class PublishTracing {
       if (appended.duplicate()) {
         trace.add("store", "repeated", "the store already has this packet ID");
       }
-      appended
-          .groups()
-          .forEach(
-              group ->
-                  trace.add(
-                      "shared-group", "queued", "added to the queue of '" + group.text() + "'"));
+      groupQueues(appended.groups(), trace);
     } else if (outcome instanceof Outcome.Refused refused) {
       trace.refused(
           "store", MessageTrace.Ending.DROPPED, refused.cause().label() + ": " + refused.why());

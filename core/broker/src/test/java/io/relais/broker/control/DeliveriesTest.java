@@ -2,6 +2,7 @@ package io.relais.broker.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.storage.Message;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -9,9 +10,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class DeliveriesTest {
+  private static Message message(int qos) {
+    return Message.of("t", new byte[0], qos, false);
+  }
+
   private static Deliveries toSession(Audience.Subscriber subscriber, int qos) {
     var recipients = new Audience(List.of(subscriber), 1, List.of(), null);
-    return new Deliveries(recipients, Map.of(), "t", qos, "publisher", null);
+    return new Deliveries(recipients, Map.of(), message(qos), "publisher");
   }
 
   @ParameterizedTest
@@ -59,9 +64,9 @@ class DeliveriesTest {
   void a_group_gets_what_a_member_may_read(
       boolean hasMember, boolean hasReader, boolean queues, int qos, String expected) {
     var recipients = new Audience(List.of(), 0, List.of("$share/g/t"), null);
-    var groups = Map.of("$share/g/t", new Deliveries.Group(hasMember, hasReader, queues));
+    var groups = Map.of("$share/g/t", new Deliveries.Group(hasMember, hasReader, queues, false));
 
-    assertThat(new Deliveries(recipients, groups, "t", qos, null, null).outcome())
+    assertThat(new Deliveries(recipients, groups, message(qos), null).outcome())
         .isEqualTo(expected);
   }
 }

@@ -130,20 +130,23 @@ class ExplainApiTest {
     return api.get("/api/v1/explain/messages?topic=t").content().at("/items/0/outcome").asString();
   }
 
-  @Test
-  void a_message_that_is_too_large_for_its_subscriber_is_not_reported_as_delivered() {
+  @ParameterizedTest
+  @CsvSource({"t,dropped", "$share/g/t,dropped", "$queue/q/t,queued"})
+  void a_message_that_is_too_large_for_its_subscriber_is_not_reported_as_delivered(
+      String filter, String outcome) {
     MqttSocket small = clients.open(MQTT_5);
     small.connect("small", options -> options.property(Property.MAXIMUM_PACKET_SIZE, 40));
-    small.subscribe("t", 1);
+    small.subscribe(filter, 1);
     String request = json("{'topic': 't', 'qos': 1, 'payload': '?'}");
 
     Api.Answer fits = api.post("/api/v1/publish", request.replace("?", "x".repeat(32)));
     Api.Answer tooLarge = api.post("/api/v1/publish", request.replace("?", "x".repeat(33)));
 
     assertThat(fits.text("outcome")).isEqualTo("delivered");
-    assertThat(tooLarge.text("outcome")).isEqualTo("dropped");
+    assertThat(tooLarge.text("outcome")).isEqualTo(outcome);
     assertThat(small.receive().payload()).hasSize(32);
     small.expectSilence();
+    assertThat(newestOutcome()).isEqualTo(outcome);
   }
 
   @Test

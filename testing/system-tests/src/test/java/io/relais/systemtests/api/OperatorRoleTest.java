@@ -35,6 +35,7 @@ class OperatorRoleTest {
       POST bridges/{name}/test
       GET clients/{clientId}/in-flight
       GET clients/{clientId}/queue
+      GET clients/{clientId}/shared-backlogs
       GET clients/{clientId}/timeline
       GET clients/{clientId}/timeline/live
       GET configuration

@@ -82,6 +82,7 @@ class RightsTest {
       DELETE clients/{clientId} | operator | clients:write
       DELETE clients/{clientId}/subscriptions | operator | clients:write
       GET clients/{clientId}/queue | operator | clients:read
+      GET clients/{clientId}/shared-backlogs | operator | clients:read
       GET devices | viewer | devices:read
       GET devices/{clientId} | viewer | devices:read
       DELETE devices/{clientId} | operator | devices:write

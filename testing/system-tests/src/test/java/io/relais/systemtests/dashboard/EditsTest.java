@@ -12,6 +12,7 @@ import com.microsoft.playwright.assertions.LocatorAssertions.ContainsTextOptions
 import com.microsoft.playwright.options.FilePayload;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
+import io.relais.testkit.Connecting;
 import io.relais.testkit.MqttSocket;
 import java.time.LocalDate;
 import java.util.List;
@@ -63,8 +64,11 @@ class EditsTest {
         json(
             "{'changes': {'bridges.up': {'url': 'mqtts://127.0.0.1:1', 'username': 'u',"
                 + " 'password': '?', 'topics': [{'filter': 't'}]}}}");
+    String webhook =
+        json(
+            "{'changes': {'webhooks': [{'name': 'w', 'url': 'https://127.0.0.1:1', 'events': ['client.connected'],"
+                + " 'headers': [{'name': 'Authorization', 'value': '?'}]}]}}");
     api.put(API + "channels/chat", channel.replace("?", "first")).is(204);
-    api.send("PATCH", API + "configuration", bridge.replace("?", "first")).is(200);
     try (Visitor visitor =
         Visitor.of(relais).signedIn().expecting(fault -> fault.contains("412"))) {
       visitor.switchTo("/alarms?tab=channels");
@@ -74,12 +78,21 @@ class EditsTest {
       assertThat(visitor.dialog()).containsText(CONFLICT);
       visitor.button("Cancel").click();
 
-      visitor.switchTo("/bridges");
-      visitor.page().waitForResponse("**/revisions*", () -> visitor.button("Edit").click());
-      api.send("PATCH", API + "configuration", bridge.replace("?", "second")).is(200);
-      visitor.button("Save").click();
-      assertThat(visitor.dialog()).containsText(CONFLICT);
+      api.send("PATCH", API + "configuration", bridge.replace("?", "first")).is(200);
+      assertConflict(visitor.switchTo("/bridges"), bridge.replace("?", "second"));
+
+      api.send("PATCH", API + "configuration", webhook.replace("?", "first")).is(200);
+      visitor.switchTo("/webhooks").page().locator("td a").first().click();
+      assertConflict(visitor, webhook.replace("?", "second"));
     }
+  }
+
+  private void assertConflict(Visitor visitor, String otherChange) {
+    visitor.page().waitForResponse("**/revisions*", () -> visitor.button("Edit").click());
+    api.send("PATCH", API + "configuration", otherChange).is(200);
+    visitor.button("Save").click();
+    assertThat(visitor.page().getByText(CONFLICT)).isVisible();
+    visitor.button("Cancel").click();
   }
 
   @Test
@@ -97,6 +110,24 @@ class EditsTest {
 
       assertThat(visitor.dialog()).containsText("Someone else changed streams.plant");
       assertThat(visitor.dialog()).containsText("older than 1d. The stream holds 2");
+    }
+  }
+
+  @Test
+  void removing_the_last_member_of_a_group_names_the_queue_of_the_group() {
+    MqttSocket worker = relais.clients().open(MQTT_5);
+    worker.connect("worker", Connecting::persistent);
+    worker.subscribe("$share/g/t", 1).disconnect();
+    soon(
+        () ->
+            Assertions.assertThat(api.get(API + "clients/worker").get("connected").asBoolean())
+                .isFalse());
+    relais.clients().connected(MQTT_5).publish("t", "1", 1).publish("t", "2", 1);
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      visitor.switchTo("/clients/worker").button("Remove session").click();
+
+      assertThat(visitor.dialog()).containsText("last persistent member of $share/g/t");
+      assertThat(visitor.dialog()).containsText("queued messages (2)");
     }
   }
 
