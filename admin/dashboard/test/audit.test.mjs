@@ -15,6 +15,7 @@ test("an entry says what was done, and to what", () => {
     ["DELETE /api/v1/clients/a%2Fb", { username: "ann" }, "Disconnected a client", "a/b"],
     ["DELETE /api/v1/clients/a?session=true", null, "Removed a session", "a"],
     ["DELETE /api/v1/keys/17", { id: "17", name: "grafana" }, "Removed an API key", "grafana"],
+    ["DELETE /api/v1/accounts/carl", { username: "carl", password: null }, "Removed an account", "carl"],
     ["DELETE /api/v1/nodes/n2/drain", null, "Resumed a node", "n2"],
     ["POST /api/v1/set-aside/sink/db/retry", null, "Retried set-aside messages", "sink db"],
     ["PATCH /api/v1/configuration", { "a.b": 1, c: 2 }, "Changed the configuration", "a.b, c"],

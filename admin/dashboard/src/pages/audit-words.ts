@@ -12,7 +12,7 @@ export function describe(entry: AuditEntry): { deed: string; subject: string | n
     .map((key) => values[key])
     .find((one) => typeof one === "string");
   const keys = action.includes(" /configuration") ? Object.keys(values).join(", ") : "";
-  const exactDeed = entry.action.endsWith("?session=true") ? words.removedSession : "password" in values && isSame({ ...values, password: null }, entry.before) && words.resetPassword;
+  const exactDeed = entry.action.endsWith("?session=true") ? words.removedSession : !!entry.after && !!values["password"] && isSame({ ...values, password: null }, entry.before) && words.resetPassword;
   const alarm = action.includes(" /alarms/") ? (entry.after as Alarm | null) : null;
   for (const [call, usualDeed] of Object.entries(words.deeds)) {
     const deed = exactDeed || (alarm && action.endsWith("/mute") && !alarm.mutedUntil ? words.unmuted : usualDeed);

@@ -59,7 +59,7 @@ function TopicChoice({ isBusy, problem, onChoose, onClose }: ChoiceProps): JSX.E
   const words = t().custom;
   const [filter, setFilter] = useState("");
   const seen = usePaged(
-    (page, signal) => call("GET /discovery/topics", { query: { ...page, filter }, signal }),
+    (page, signal) => call("GET /discovery/topics", { query: { ...page, filter: filter.trim() }, signal }),
     [filter],
     2_000,
   );

@@ -59,7 +59,7 @@ export function Control({ of, device, entity, name, state, refresh }: Props): JS
         toast(words.commandSent);
       }
     };
-    await (of.confirmed ? act() : confirm({ title: words.confirmTitle(cut(name)), text: <Commands of={of} value={value} />, verb: words.confirmVerb, act }));
+    await (of.confirmed ? act() : confirm({ title: words.confirmTitle(cut(name)), text: <Commands of={of} value={level === undefined ? value : `${level}\u00a0%`} />, verb: words.confirmVerb, act }));
   });
   const actions = [...new Set(of.commands.map((one) => one.action))];
   const { value } = state;

@@ -1,9 +1,10 @@
 import type { JSX } from "preact";
 import { type Signal, signal } from "@preact/signals";
 import { call, Failure } from "../../api/call";
+import { isSame } from "../../api/same";
 import { may } from "../../api/session";
 import type { DeviceBelongings } from "../../api/types";
-import { nullIfNotFound } from "../../api/versions";
+import { conflict, nullIfNotFound } from "../../api/versions";
 import { t } from "../../text";
 import { num } from "../../text/format";
 import { CheckField, confirm, cut, Notice, said, toast } from "../../ui";
@@ -49,7 +50,13 @@ export async function removeDevice({ id }: { id: string }): Promise<boolean> {
     title: t().telemetry.removeOne(cut(device.name)),
     text: <RemovalOptions device={device} choice={choice} />,
     verb: t().common.remove,
-    act: () => removeWith(device, choice.value),
+    async act() {
+      const current = await belongingsOf(id);
+      if (current && !isSame(current, device)) {
+        throw conflict(words.changedMeanwhile);
+      }
+      await removeWith(device, choice.value);
+    },
     done: device.announced ? words.done : undefined,
   });
 }

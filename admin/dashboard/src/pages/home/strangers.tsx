@@ -45,7 +45,7 @@ export function Strangers(): JSX.Element {
   const words = t().home;
   const [typed, setPattern] = useState("");
   const pattern = typed.trim();
-  const settings = useAsked((signal) => call("GET /discovery/settings", { signal }), []);
+  const settings = useAsked((signal) => call("GET /discovery/settings", { signal }), [], 5_000);
   const found = useAsked(
     async (signal) => (pattern ? call("GET /discovery/devices", { query: { strangers: pattern, limit: SHOWN_MAX }, signal }) : null),
     [pattern],

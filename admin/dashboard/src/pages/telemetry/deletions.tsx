@@ -1,5 +1,5 @@
 import { Eraser } from "lucide";
-import { call } from "../../api/call";
+import { call, send } from "../../api/call";
 import { may } from "../../api/session";
 import type { PendingDeletion } from "../../api/types";
 import { useAction, useAsked } from "../../api/use";
@@ -32,7 +32,7 @@ export function PendingDeletions({ measurement, revision }: { measurement?: stri
       text: `${amount(pending)} ${words.cannotUndo}`,
       verb: words.delete,
       async act() {
-        await call("POST /history/expire", { query: { measurement: pending.measurement } });
+        await send("POST /history/expire", { query: { measurement: pending.measurement } }); // its 200 has no body
         asked.refresh();
       },
     });

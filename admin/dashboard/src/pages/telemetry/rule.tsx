@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
 import { ChartLine, Pencil, SearchX, Trash2 } from "lucide";
 import { call } from "../../api/call";
+import { unchanged } from "../../api/versions";
 import { may } from "../../api/session";
 import type { RuleDefinition, TelemetryRule } from "../../api/types";
 import { useAsked } from "../../api/use";
@@ -54,8 +55,11 @@ export default function Rule({ name = "" }: Record<string, string>) {
   const stored = useStoredFields(name);
   const [editing, setEditing] = useState(false);
   const remove = async () => {
-    const act = () => call("DELETE /rules/{name}", { path: { name } });
     const alarms = (rule?.definition.alarms ?? []).map((one) => one.name);
+    const act = async () => {
+      const basedOn = await unchanged(call("GET /rules/{name}", { path: { name } }), alarms, (now) => (now.alarms ?? []).map((one) => one.name));
+      await call("DELETE /rules/{name}", { path: { name }, basedOn });
+    };
     const lost = alarms.length > 0 ? ` ${words.removeRuleAlarms(num(alarms.length), cut(alarms.join(", "), 300))}` : "";
     const warning = <DeclaredWarning kind="data-rules" name={name} />;
     if (await confirm({ title: words.removeOne(name), text: words.removeRuleText + lost, warning, verb: t().common.remove, act })) {

@@ -17,7 +17,7 @@ export const diagnostics = {
   usernameUnknown: "Relais does not keep the user name of a refused login. Enter the one that the device sends.",
   publishVerdicts: {
     delivered: "The message would be delivered.",
-    queued: "The message would be queued for offline clients. No client would receive it now.",
+    queued: "The message would be queued. No client would receive it now.",
     republished: "republished",
     "no-subscriber": "No client would receive the message, because no subscription matches.",
     denied: "The message would be refused.",
@@ -27,7 +27,7 @@ export const diagnostics = {
   connectVerdicts: { allowed: "The client could connect.", denied: "The client would be refused." },
   pastVerdicts: {
     delivered: "The message was delivered.",
-    queued: "The message was queued. Subscribers get it from their queues, at once if they are connected.",
+    queued: "The message was queued for its subscribers.",
     "no-subscriber": "No client received the message, because no subscription matched.",
     denied: "The message was refused.",
     dropped: "The message was dropped.",
@@ -76,6 +76,7 @@ export const diagnostics = {
     deliver: "Delivery",
     queue: "Queue",
     size: "Size",
+    tenant: "Tenant",
     "client-id": "Client ID",
     "shared-group": "Shared subscription",
     acknowledge: "Acknowledgement",

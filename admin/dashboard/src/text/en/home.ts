@@ -70,6 +70,7 @@ export const home = {
   noRemovedDevices: "No removed device has tiles, data rules or alarms left.",
   removal: {
     effect: "This ends the device’s alarms and deletes its retained discovery messages, so Home Assistant forgets it too. The device returns if it is announced again.",
+    changedMeanwhile: "This device or what belongs to it has changed meanwhile. Nothing was removed. Close this dialog and open it again.",
     leftoverEffect: "This device is no longer announced.",
     alsoRemove: "Also remove",
     tiles: "Tiles",

@@ -38,7 +38,7 @@ export const values = {
     open: "Open",
     stop: "Stop",
     close: "Close",
-    level: "Set to 50 %",
+    level: "Set a level, such as 50 %",
   },
   confirmTitle: (name: string): string => `Confirm the commands of ${name}`,
   confirmText:

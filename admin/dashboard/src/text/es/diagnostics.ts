@@ -20,7 +20,7 @@ export const diagnostics: typeof English = {
   usernameUnknown: "Relais no guarda el nombre de usuario de un inicio de sesión rechazado. Escriba el que envía el dispositivo.",
   publishVerdicts: {
     delivered: "El mensaje se entregaría.",
-    queued: "El mensaje quedaría en cola para los clientes desconectados. Ningún cliente lo recibiría ahora.",
+    queued: "El mensaje quedaría en cola. Ningún cliente lo recibiría ahora.",
     republished: "republicado",
     "no-subscriber": "Ningún cliente recibiría el mensaje, porque ninguna suscripción coincide.",
     denied: "El mensaje se rechazaría.",
@@ -30,7 +30,7 @@ export const diagnostics: typeof English = {
   connectVerdicts: { allowed: "El cliente podría conectarse.", denied: "El cliente sería rechazado." },
   pastVerdicts: {
     delivered: "El mensaje se entregó.",
-    queued: "El mensaje se puso en cola. Los suscriptores lo reciben desde su cola, de inmediato si están conectados.",
+    queued: "El mensaje se puso en cola para sus suscriptores.",
     "no-subscriber": "Ningún cliente recibió el mensaje, porque ninguna suscripción coincidía.",
     denied: "El mensaje se rechazó.",
     dropped: "El mensaje se descartó.",
@@ -79,6 +79,7 @@ export const diagnostics: typeof English = {
     deliver: "Entrega",
     queue: "Cola",
     size: "Tamaño",
+    tenant: "Inquilino",
     "client-id": "ID de cliente",
     "shared-group": "Suscripción compartida",
     acknowledge: "Confirmación",

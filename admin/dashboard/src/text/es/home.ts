@@ -71,6 +71,7 @@ export const home: Text["home"] = {
   noRemovedDevices: "Ningún dispositivo quitado conserva tarjetas, reglas de datos o alarmas.",
   removal: {
     effect: "Esto termina las alarmas del dispositivo y borra sus mensajes de descubrimiento retenidos, así que Home Assistant también lo olvida. El dispositivo vuelve si se anuncia de nuevo.",
+    changedMeanwhile: "Este dispositivo o lo que le pertenece cambió mientras tanto. No se eliminó nada. Cierre este diálogo y vuelva a abrirlo.",
     leftoverEffect: "Este dispositivo ya no se anuncia.",
     alsoRemove: "Eliminar también",
     tiles: "Tarjetas",

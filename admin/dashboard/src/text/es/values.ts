@@ -39,7 +39,7 @@ export const values: Text["values"] = {
     open: "Abrir",
     stop: "Detener",
     close: "Cerrar",
-    level: "Poner al 50 %",
+    level: "Fijar un nivel, por ejemplo el 50 %",
   },
   confirmTitle: (name: string): string => `Confirmar las órdenes de ${name}`,
   confirmText:

@@ -21,7 +21,7 @@ export const diagnostics: typeof English = {
   usernameUnknown: "Relais ne conserve pas le nom d’utilisateur d’une connexion refusée. Saisissez celui que l’appareil envoie.",
   publishVerdicts: {
     delivered: "Le message serait distribué.",
-    queued: "Le message serait mis en file pour les clients hors ligne. Aucun client ne le recevrait maintenant.",
+    queued: "Le message serait mis en file. Aucun client ne le recevrait maintenant.",
     republished: "republié",
     "no-subscriber": "Aucun client ne recevrait le message, car aucun abonnement ne correspond.",
     denied: "Le message serait refusé.",
@@ -31,7 +31,7 @@ export const diagnostics: typeof English = {
   connectVerdicts: { allowed: "Le client pourrait se connecter.", denied: "Le client serait refusé." },
   pastVerdicts: {
     delivered: "Le message a été distribué.",
-    queued: "Le message a été mis en file d’attente. Les abonnés le reçoivent depuis leur file, aussitôt s’ils sont connectés.",
+    queued: "Le message a été mis en file d’attente pour ses abonnés.",
     "no-subscriber": "Aucun client n’a reçu le message, car aucun abonnement ne correspondait.",
     denied: "Le message a été refusé.",
     dropped: "Le message a été écarté.",
@@ -80,6 +80,7 @@ export const diagnostics: typeof English = {
     deliver: "Distribution",
     queue: "File",
     size: "Taille",
+    tenant: "Locataire",
     "client-id": "ID client",
     "shared-group": "Abonnement partagé",
     acknowledge: "Acquittement",

@@ -71,6 +71,7 @@ export const home: Text["home"] = {
   noRemovedDevices: "Aucun appareil retiré n’a encore de tuiles, de règles de données ou d’alarmes.",
   removal: {
     effect: "Les alarmes de l’appareil prennent fin et ses messages de découverte retenus sont supprimés : Home Assistant l’oublie aussi. L’appareil revient s’il est de nouveau annoncé.",
+    changedMeanwhile: "Cet appareil ou ce qui lui appartient a changé entre-temps. Rien n’a été supprimé. Fermez cette fenêtre, puis rouvrez-la.",
     leftoverEffect: "Cet appareil n’est plus annoncé.",
     alsoRemove: "Supprimer aussi",
     tiles: "Tuiles",

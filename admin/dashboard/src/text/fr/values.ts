@@ -39,7 +39,7 @@ export const values: Text["values"] = {
     open: "Ouvrir",
     stop: "Arrêter",
     close: "Fermer",
-    level: "Régler à 50 %",
+    level: "Régler un niveau, par exemple 50 %",
   },
   confirmTitle: (name: string): string => `Confirmer les commandes de ${name}`,
   confirmText:

@@ -65,11 +65,24 @@ public record Deliveries(
                 .filter(bytesMax -> isTooLarge(message, message.qos(), bytesMax))
                 .count();
         boolean isTooLarge = members > 0 && members == tooSmall;
-        groups.put(
-            text, new Group(members > 0, members > denied, queues.contains(group), isTooLarge));
+        boolean isKept =
+            queues.contains(group) && (!isTooLarge || awaitsMember(broker, group, local));
+        groups.put(text, new Group(members > 0, members > denied, isKept, isTooLarge));
       }
     }
     return new Deliveries(recipients, groups, message, by);
+  }
+
+  /// Whether a group keeps a message that all connected members refuse for a member that is away.
+  private static boolean awaitsMember(
+      Administration broker, SubscriptionFilter group, List<String> connected) {
+    long persistent =
+        connected.stream()
+            .map(clientId -> BrokerAnswers.await(broker.clients().get(clientId)))
+            .filter(client -> client != null && client.persistent())
+            .count();
+    return group.kind() == SubscriptionFilter.Kind.QUEUE
+        || persistent < broker.store().durable().persistentMembers(group);
   }
 
   private static boolean isTooLarge(Message message, int qos, @Nullable Integer bytesMax) {

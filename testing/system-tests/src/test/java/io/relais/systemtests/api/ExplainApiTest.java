@@ -150,6 +150,24 @@ class ExplainApiTest {
   }
 
   @Test
+  void a_message_that_is_too_large_for_a_group_is_queued_only_for_a_member_that_is_away() {
+    MqttSocket small = clients.open(MQTT_5);
+    small.connect(
+        "small", options -> options.persistent().property(Property.MAXIMUM_PACKET_SIZE, 40));
+    small.subscribe("$share/g/t", 1);
+    String request = json("{'topic': 't', 'qos': 1, 'payload': '" + "x".repeat(33) + "'}");
+    assertThat(api.post("/api/v1/publish", request).text("outcome")).isEqualTo("dropped");
+    await().until(() -> api.get("/api/v1/drops").body().contains("too-large"));
+
+    MqttSocket away = clients.open(MQTT_5);
+    away.connect("away", Connecting::persistent);
+    away.subscribe("$share/g/t", 1).disconnect();
+    await().until(() -> !api.get("/api/v1/clients/away").get("connected").asBoolean());
+
+    assertThat(api.post("/api/v1/publish", request).text("outcome")).isEqualTo("queued");
+  }
+
+  @Test
   void a_connected_client_is_explained_with_its_user_and_keeps_its_id() {
     api.post("/api/v1/users", json("{'username': 'ann', 'password': 'anns password'}")).is(201);
     api.post("/api/v1/users", json("{'username': 'ben', 'password': 'bens password'}")).is(201);

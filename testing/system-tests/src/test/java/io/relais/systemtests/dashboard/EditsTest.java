@@ -176,6 +176,22 @@ class EditsTest {
   }
 
   @Test
+  void a_pending_deletion_is_applied_from_the_page_of_its_rule() {
+    api.put(API + "rules/home", json("{'database': true}")).is(204);
+    long old = LocalDate.now(UTC).minusDays(20).atStartOfDay(UTC).toEpochSecond();
+    api.post("/write?db=home&precision=s", "cpu load=1 " + old + "\ncpu load=2").is(204);
+    soon(() -> Assertions.assertThat(api.get(API + "history/latest").get("items")).isNotEmpty());
+    api.put(API + "rules/home", json("{'database': true, 'retentionSeconds': 864000}")).is(204);
+    try (Visitor visitor = Visitor.of(relais).signedIn()) {
+      visitor.switchTo("/rules/home").button("Delete now").click();
+      visitor.dialog().locator("[type=submit]").click();
+
+      assertThat(visitor.dialog()).isHidden();
+      assertThat(visitor.button("Delete now")).isHidden();
+    }
+  }
+
+  @Test
   void a_file_is_imported_after_its_preview() {
     api.put(API + "rules/air", json("{'filter': 'air/{room}'}")).is(204);
     String csv =
