@@ -57,7 +57,9 @@ export function useSecretsCheck(): SecretsCheck {
     const known = (await opened).items[0]?.number ?? 0;
     const { items } = await call("GET /configuration/revisions");
     const changes = items.filter((revision) => revision.number > known).flatMap((revision) => revision.changes);
-    if (changes.some((change) => keys.some((key) => change.key.startsWith(`${key}.`)) && change.before === change.after)) {
+    if (
+      changes.some((change) => keys.some((key) => change.key.startsWith(`${key}.`)) && change.before === change.after)
+    ) {
       throw changedMeanwhile();
     }
   };

@@ -3,6 +3,7 @@ import { call } from "../api/call";
 import { may } from "../api/session";
 import type { PausedBacklog } from "../api/types";
 import { all, type Asked, useAsked } from "../api/use";
+import { conflict } from "../api/versions";
 import { t } from "../text";
 import { bytes, num } from "../text/format";
 import { Button, Card, type Column, confirm, cut, Name, Table, toast } from "../ui";
@@ -37,6 +38,22 @@ export function PausedBacklogs(selection: Selection) {
       text: <p>{words.discardText(cut(label(backlog)), num(backlog.messages))}</p>,
       verb: t().telemetry.delete,
       act: async () => {
+        const { items } = await all(
+          (query) => call("GET /backlogs", { query }),
+          Infinity,
+          new AbortController().signal,
+        );
+        if (
+          items.some(
+            (now) =>
+              now.kind === backlog.kind &&
+              label(now) === label(backlog) &&
+              now.filter === backlog.filter &&
+              now.messages > backlog.messages,
+          )
+        ) {
+          throw conflict(t().entries.deletesMore);
+        }
         const result = await call("DELETE /backlogs/{kind}/{name}", {
           path: { kind: backlog.kind, name: backlog.name },
           query: { destination: backlog.destination ?? undefined, filter: backlog.filter ?? undefined },

@@ -125,7 +125,7 @@ function AddFilter({ first, onClose, onDone }: { first: string; onClose(): void;
   const words = t().messages;
   const [filter, setFilter] = useState(first);
   const add = useAction(async () => {
-    await call("POST /topic-metrics", { body: { filter } });
+    await call("POST /topic-metrics", { body: { filter: filter.trim() } });
   });
   const atField = add.failure?.at("filter");
   return (

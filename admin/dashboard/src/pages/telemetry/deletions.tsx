@@ -3,12 +3,14 @@ import { call, send } from "../../api/call";
 import { may } from "../../api/session";
 import type { PendingDeletion } from "../../api/types";
 import { useAction, useAsked } from "../../api/use";
+import { conflict } from "../../api/versions";
 import { t } from "../../text";
 import { dateTime, num } from "../../text/format";
 import { Button, confirm, cut, Notice, Problem, toast } from "../../ui";
 import { bounds, type Choice, queryOf, type Range } from "./view";
 
 const NOTICES_MAX = 3;
+const DRIFT_MILLIS_MAX = 3_600_000;
 const REFRESH_MILLIS = 10_000;
 
 /** Warns of the data that a shorter retention or a jump of the clock is about to delete. */
@@ -32,6 +34,12 @@ export function PendingDeletions({ measurement, revision }: { measurement?: stri
       text: `${amount(pending)} ${words.cannotUndo}`,
       verb: words.delete,
       async act() {
+        // The end of the expired data moves with the clock, but jumps if the retention changes again.
+        const { items } = await call("GET /history/pending-deletions");
+        const latestEnd = Date.parse(pending.to) + DRIFT_MILLIS_MAX;
+        if (items.some((now) => now.measurement === pending.measurement && Date.parse(now.to) > latestEnd)) {
+          throw conflict(t().entries.deletesMore);
+        }
         await send("POST /history/expire", { query: { measurement: pending.measurement } }); // its 200 has no body
         asked.refresh();
       },

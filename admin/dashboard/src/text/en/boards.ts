@@ -28,7 +28,8 @@ export const boards = {
   removeTile: "Remove tile",
   undoRemoval: "Undo removal",
   removeBoard: "Remove board",
-  removeBoardText: (tiles: string) => `Number of tiles that are deleted: ${tiles}. If the board has a read-only link, it is revoked. Recorded history is kept.`,
+  removeBoardText: (tiles: string) =>
+    `Number of tiles that are deleted: ${tiles}. If the board has a read-only link, it is revoked. Recorded history is kept.`,
   startPage: "Start page",
   link: "Read-only link",
   linkAbout:

@@ -3,6 +3,7 @@ export const entries = {
   edit: (name: string) => `Edit ${name}`,
   saved: "The change has been saved.",
   changedMeanwhile: "Someone else changed this entry while you were editing. Close the form and open it again.",
+  deletesMore: "This would now delete more than is shown here. Nothing was deleted. Close this dialog and open it again.",
   forFile:
     "This list cannot be saved from the dashboard. The form validates your entry and generates YAML for the configuration file.",
   wholeList:

@@ -41,7 +41,7 @@ export const messages = {
     `This deletes the message to ${topic} (${size}). It will not be published.`,
   canceledDelayed: "The message was cancelled",
 
-  slowAbout: "Subscribers that were slow to acknowledge messages in the last few minutes, or whose queue grew.",
+  slowAbout: "Subscribers that were slow to acknowledge messages in the last few minutes, or whose queue grew. Each node lists only its slowest, 100 by default (metrics.slow-subscribers.count).",
   slowViews: { latency: "By latency", growth: "By growth" },
   latency: "Latency",
   times: "Late messages",
@@ -169,7 +169,7 @@ export const messages = {
   refusedToo: (total: string) =>
     `Messages refused since startup: ${total}. Messages denied by access rules are not counted as dropped.`,
   noDrops: "No dropped messages",
-  noDropsText: "Messages may still be queued for clients.",
+  noDropsText: "Messages may still be queued for clients. QoS 0 messages that offline clients miss are not counted.",
   noRecordsLike: "No matching records",
   noRecordsLikeText: "The records are only a sample, and are lost when the node stops. The counts above are complete.",
 

@@ -29,7 +29,8 @@ export const boards: Text["boards"] = {
   removeTile: "Quitar el mosaico",
   undoRemoval: "Deshacer la eliminación",
   removeBoard: "Eliminar el tablero",
-  removeBoardText: (tiles) => `Número de mosaicos que se eliminan: ${tiles}. Si el tablero tiene un enlace de solo lectura, se revoca. El historial se conserva.`,
+  removeBoardText: (tiles) =>
+    `Número de mosaicos que se eliminan: ${tiles}. Si el tablero tiene un enlace de solo lectura, se revoca. El historial se conserva.`,
   startPage: "Página de inicio",
   link: "Enlace de solo lectura",
   linkAbout: "Con un enlace, una tableta muestra este tablero sin cuenta. El enlace solo se ve una vez.",

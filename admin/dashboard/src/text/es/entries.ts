@@ -5,6 +5,7 @@ export const entries: typeof English = {
   saved: "Se ha guardado el cambio.",
   changedMeanwhile:
     "Otra persona cambió esta entrada mientras usted la editaba. Cierre el formulario y vuelva a abrirlo.",
+  deletesMore: "Ahora se eliminaría más de lo que se indica aquí. No se eliminó nada. Cierre este diálogo y vuelva a abrirlo.",
   forFile:
     "Esta lista no se puede guardar desde el panel. El formulario valida su entrada y genera el YAML para el archivo de configuración.",
   wholeList:

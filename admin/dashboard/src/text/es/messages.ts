@@ -41,7 +41,7 @@ export const messages: typeof English = {
   cancelDelayedText: (topic, size) => `Se elimina el mensaje para ${topic} (${size}). No se publicará.`,
   canceledDelayed: "El mensaje se anuló",
 
-  slowAbout: "Suscriptores que tardaron en confirmar en los últimos minutos, o cuya cola creció.",
+  slowAbout: "Suscriptores que tardaron en confirmar en los últimos minutos, o cuya cola creció. Cada nodo lista solo los más lentos, 100 de forma predeterminada (metrics.slow-subscribers.count).",
   slowViews: { latency: "Por latencia", growth: "Por crecimiento" },
   latency: "Latencia",
   times: "Mensajes tardíos",
@@ -168,7 +168,7 @@ export const messages: typeof English = {
   searchClient: "El destinatario o el emisor es…",
   refusedToo: (total) => `Mensajes rechazados desde el arranque: ${total}. Los que deniegan las reglas de acceso no se cuentan aquí.`,
   noDrops: "No se ha descartado ningún mensaje",
-  noDropsText: "Aún puede haber mensajes en las colas de los clientes.",
+  noDropsText: "Aún puede haber mensajes en las colas de los clientes. No se cuentan los mensajes QoS 0 que pierden los clientes desconectados.",
   noRecordsLike: "Ningún registro coincide",
   noRecordsLikeText:
     "Los registros son solo una muestra y se pierden cuando el nodo se detiene. Los recuentos de arriba están completos.",

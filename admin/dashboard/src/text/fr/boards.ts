@@ -30,7 +30,8 @@ export const boards: Text["boards"] = {
   removeTile: "Retirer la tuile",
   undoRemoval: "Annuler le retrait",
   removeBoard: "Supprimer le tableau",
-  removeBoardText: (tiles) => `Nombre de tuiles supprimées\u00a0: ${tiles}. Si le tableau a un lien en lecture seule, il est révoqué. L’historique est conservé.`,
+  removeBoardText: (tiles) =>
+    `Nombre de tuiles supprimées\u00a0: ${tiles}. Si le tableau a un lien en lecture seule, il est révoqué. L’historique est conservé.`,
   startPage: "Page d’accueil",
   link: "Lien en lecture seule",
   linkAbout: "Avec un lien, une tablette affiche ce tableau sans compte. Vous ne voyez le lien qu’une fois.",

@@ -4,6 +4,7 @@ export const entries: typeof English = {
   edit: (name) => `Modifier ${name}`,
   saved: "La modification a été enregistrée.",
   changedMeanwhile: "Quelqu’un d’autre a modifié cette entrée entre-temps. Fermez le formulaire, puis rouvrez-le.",
+  deletesMore: "Cela supprimerait maintenant plus que ce qui est indiqué ici. Rien n’a été supprimé. Fermez cette fenêtre, puis rouvrez-la.",
   forFile:
     "Cette liste ne peut pas être enregistrée depuis le tableau de bord. Le formulaire valide votre entrée et génère le YAML pour le fichier de configuration.",
   wholeList:

@@ -41,7 +41,7 @@ export const messages: typeof English = {
   cancelDelayedText: (topic, size) => `Cela supprime le message pour ${topic} (${size}). Il ne sera pas publié.`,
   canceledDelayed: "Le message a été annulé",
 
-  slowAbout: "Les abonnés qui ont tardé à acquitter ces dernières minutes, ou dont la file d’attente a grandi.",
+  slowAbout: "Les abonnés qui ont tardé à acquitter ces dernières minutes, ou dont la file d’attente a grandi. Chaque nœud ne liste que les plus lents, 100 par défaut (metrics.slow-subscribers.count).",
   slowViews: { latency: "Par latence", growth: "Par croissance" },
   latency: "Latence",
   times: "Messages en retard",
@@ -168,7 +168,7 @@ export const messages: typeof English = {
   searchClient: "Le destinataire ou l’émetteur est…",
   refusedToo: (total) => `Messages refusés depuis le démarrage : ${total}. Ceux que les règles d’accès interdisent ne sont pas comptés ici.`,
   noDrops: "Aucun message n’a été écarté",
-  noDropsText: "Des messages peuvent encore attendre dans les files des clients.",
+  noDropsText: "Des messages peuvent encore attendre dans les files des clients. Les messages QoS 0 manqués par des clients hors ligne ne sont pas comptés.",
   noRecordsLike: "Aucun relevé trouvé",
   noRecordsLikeText:
     "Les relevés ne sont qu’un échantillon, perdu à l’arrêt du nœud. Les totaux ci-dessus sont complets.",

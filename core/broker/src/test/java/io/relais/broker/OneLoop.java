@@ -217,7 +217,7 @@ public final class OneLoop implements AutoCloseable {
             new Rates(RatesConfiguration.OFF, 1, 100, false));
     applied =
         new AppliedMessages(
-            parts.distributor(), new LoopBackpressure(loop.budgets().ofNode()), unused -> {});
+            parts.distributor(), new LoopBackpressure(loop.budgets().ofNode()), _ -> {});
     parts.distributor().start(distributors);
     dispatchers.start(remote, state.durable());
   }

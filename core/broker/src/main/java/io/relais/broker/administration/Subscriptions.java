@@ -415,15 +415,20 @@ public final class Subscriptions {
     return clientsWhere(clientIds, outbound -> outbound.holdsBack(topic));
   }
 
-  /// Returns the subset of these clients that receive no more QoS 1 and 2 messages, because they do
-  /// not acknowledge any.
-  public CompletableFuture<Set<String>> stalled(List<String> clientIds) {
-    return clientsWhere(clientIds, outbound -> outbound.flow().isStalled());
-  }
+  /// What limits the messages that a connected client can receive.
+  ///
+  /// @param isStalled whether its in-flight window is full of messages whose acknowledgements are
+  ///   long overdue
+  /// @param packetBytesMax its Maximum Packet Size
+  public record Reception(boolean isStalled, int packetBytesMax) {}
 
-  /// Returns the Maximum Packet Size of each of these clients that is connected to this node.
-  public CompletableFuture<Map<String, Integer>> packetBytesMax(List<String> clientIds) {
-    return adminExecutor.querySessions(clientIds, session -> session.outbound().packetBytesMax());
+  /// Omits the clients that are not connected to this node.
+  public CompletableFuture<Map<String, Reception>> receptions(List<String> clientIds) {
+    return adminExecutor.querySessions(
+        clientIds,
+        session ->
+            new Reception(
+                session.outbound().flow().isStalled(), session.outbound().packetBytesMax()));
   }
 
   private CompletableFuture<Set<String>> clientsWhere(

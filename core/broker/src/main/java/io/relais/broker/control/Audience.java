@@ -1,6 +1,7 @@
 package io.relais.broker.control;
 
 import io.relais.broker.administration.Administration;
+import io.relais.broker.administration.Subscriptions.Reception;
 import io.relais.broker.view.Recipients;
 import io.relais.protocol.SubscriptionFilter;
 import java.util.ArrayList;
@@ -47,22 +48,22 @@ public record Audience(
     List<String> ids = found.sessions().stream().map(Recipients.Recipient::clientId).toList();
     Set<String> heldBack =
         BrokerAnswers.await(broker.subscriptions().withoutPermission(ids, topic));
-    Set<String> stalled = BrokerAnswers.await(broker.subscriptions().stalled(ids));
-    Map<String, Integer> sizes = BrokerAnswers.await(broker.subscriptions().packetBytesMax(ids));
+    Map<String, Reception> receptions = BrokerAnswers.await(broker.subscriptions().receptions(ids));
     List<Subscriber> sessions = new ArrayList<>();
     for (Recipients.Recipient recipient : found.sessions()) {
       List<Match> matches =
           recipient.subscriptions().stream()
               .map(s -> new Match(s.filter().text(), s.qos(), s.noLocal()))
               .toList();
+      Reception reception = receptions.get(recipient.clientId());
       sessions.add(
           new Subscriber(
               recipient.clientId(),
               matches,
               recipient.connected(),
               recipient.deniedOffline() || heldBack.contains(recipient.clientId()),
-              stalled.contains(recipient.clientId()),
-              sizes.get(recipient.clientId())));
+              reception != null && reception.isStalled(),
+              reception == null ? null : reception.packetBytesMax()));
     }
     return new Audience(
         sessions,

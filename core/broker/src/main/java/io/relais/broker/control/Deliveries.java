@@ -5,7 +5,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.relais.api.Explanation.Step;
 import io.relais.broker.administration.Administration;
-import io.relais.broker.outbound.PublishSize;
+import io.relais.broker.limit.PublishSize;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Message;
 import io.relais.storage.QueueEntry;
@@ -61,8 +61,8 @@ public record Deliveries(
         int denied =
             BrokerAnswers.await(broker.subscriptions().withoutPermission(local, topic)).size();
         long tooSmall =
-            BrokerAnswers.await(broker.subscriptions().packetBytesMax(local)).values().stream()
-                .filter(bytesMax -> isTooLarge(message, message.qos(), bytesMax))
+            BrokerAnswers.await(broker.subscriptions().receptions(local)).values().stream()
+                .filter(member -> isTooLarge(message, message.qos(), member.packetBytesMax()))
                 .count();
         boolean isTooLarge = members > 0 && members == tooSmall;
         boolean isKept =

@@ -517,7 +517,7 @@ public final class Explainer {
         request.username() == null && request.address() == null && request.listener() == null;
     Client connected = hasOnlyId ? connected(request.clientId(), steps) : null;
     if (connected != null && broker.store().hasQuorum()) {
-      return admit(connected, steps);
+      return admit(connected, true, steps);
     }
     Listener listener = listener(request.listener());
     steps.add(
@@ -603,11 +603,11 @@ public final class Explainer {
       steps.add(new Step("tenant", "denied", "the tenant has reached its connection limit"));
       return new Explanation("denied", steps);
     }
-    return admit(client, steps);
+    return admit(client, false, steps);
   }
 
   /// Explains the checks that follow the login.
-  private Explanation admit(Client client, List<Step> steps) {
+  private Explanation admit(Client client, boolean hasSession, List<Step> steps) {
     Rules rules = authorization.rules();
     Client withGroups = reportGroups(client, steps);
     Rules.Decision decision = rules.onConnect(withGroups);
@@ -615,7 +615,7 @@ public final class Explainer {
     boolean allowed =
         isAllowed(decision, false, rules, noRuleReason, steps)
             && policiesAllow(steps, (policy, later) -> policy.mayConnect(client, later))
-            && mayHaveSession(withGroups, rules, steps);
+            && (hasSession || mayHaveSession(withGroups, rules, steps));
     return new Explanation(allowed ? "allowed" : "denied", steps);
   }
 

@@ -3,6 +3,7 @@ package io.relais.broker.outbound;
 import io.relais.broker.client.ClientMemory;
 import io.relais.broker.client.ConnectionControl;
 import io.relais.broker.client.SessionStatus;
+import io.relais.broker.limit.PublishSize;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.Outbox;
 import io.relais.broker.routing.Delivery;

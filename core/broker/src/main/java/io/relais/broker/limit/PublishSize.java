@@ -1,4 +1,4 @@
-package io.relais.broker.outbound;
+package io.relais.broker.limit;
 
 import io.relais.protocol.PacketEncoder;
 import io.relais.storage.Message;
