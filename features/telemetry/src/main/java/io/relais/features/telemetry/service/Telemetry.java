@@ -389,7 +389,7 @@ public final class Telemetry implements AutoCloseable {
   /// Makes a query right after the start wait for the gaps that the start finds.
   public void awaitLossCheck() {
     try {
-      await(List.of(() -> !lossCheck.isPending() || isHistoryPaused()));
+      await(List.of(() -> !lossCheck.isPending() || isHistoryPaused()), CATCH_UP_TIMEOUT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -462,10 +462,15 @@ public final class Telemetry implements AutoCloseable {
   }
 
   private void await(List<BooleanSupplier> conditions) throws InterruptedException {
+    await(conditions, FLUSH_TIMEOUT);
+  }
+
+  private void await(List<BooleanSupplier> conditions, Duration timeout)
+      throws InterruptedException {
     List<BooleanSupplier> left = new ArrayList<>(conditions);
     long start = clock.nanos();
     left.removeIf(BooleanSupplier::getAsBoolean);
-    while (!left.isEmpty() && clock.nanos() - start < FLUSH_TIMEOUT.toNanos()) {
+    while (!left.isEmpty() && clock.nanos() - start < timeout.toNanos()) {
       Thread.sleep(FLUSH_POLL);
       left.removeIf(BooleanSupplier::getAsBoolean);
     }
